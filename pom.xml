@@ -539,7 +539,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs>
-                <!-- A library's patch release may deprecate something, and must still build. bin/lint reports that. -->
+                <!-- A library's patch release may deprecate something, and must still build. scripts/lint reports that. -->
                 <arg>-Xlint:all,-deprecation,-removal,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic,-this-escape</arg>
                 <arg>-Xmaxwarns</arg>
                 <arg>500</arg>
@@ -556,7 +556,7 @@
             </configuration>
           </plugin>
           <plugin>
-            <!-- For bin/lint. Error Prone and NullAway make the compiler four times slower, so the build leaves them out. -->
+            <!-- For scripts/lint. Error Prone and NullAway make the compiler four times slower, so the build leaves them out. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>

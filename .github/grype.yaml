@@ -5,7 +5,7 @@ fail-on-severity: high
 by-cve: true
 ignore:
   # The Netty in gRPC's jar, which the peer port and kvctl use. The location keeps these rules away from the etcd port's
-  # Netty (bin/lib/release/embedded-libraries.jq). The version ends them when gRPC brings another Netty.
+  # Netty (scripts/lib/release/embedded-libraries.jq). The version ends them when gRPC brings another Netty.
   - vulnerability: GHSA-8352-h356-c9qh # CVE-2026-93492
     package: &shaded {version: 4.2.17.Final, location: /grpc-netty-shaded}
     reason: >-

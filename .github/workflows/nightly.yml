@@ -21,7 +21,7 @@ jobs:
       - run: gh release download v1.8.0 --repo tlaplus/tlaplus --pattern tla2tools.jar --dir "$RUNNER_TEMP"
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: TLA2TOOLS=$RUNNER_TEMP/tla2tools.jar bin/tlc
+      - run: TLA2TOOLS=$RUNNER_TEMP/tla2tools.jar scripts/tlc
 
   injected-faults:
     runs-on: ubuntu-24.04
@@ -29,7 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
-      - run: bin/planted-faults
+      - run: scripts/planted-faults
 
   trial-release:
     strategy:

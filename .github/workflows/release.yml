@@ -47,7 +47,7 @@ jobs:
           while IFS= read -r maintainer; do
             [ -z "$maintainer" ] || options+=(--maintainer "$maintainer")
           done <<<"${MAINTAINERS//$'\r'/}"
-          bin/release "${GITHUB_REF_NAME#v}" --without-tests --unsigned --image "$IMAGE" "${options[@]}" \
+          scripts/release "${GITHUB_REF_NAME#v}" --without-tests --unsigned --image "$IMAGE" "${options[@]}" \
             --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --out "$RUNNER_TEMP/release"
         env:
           MAINTAINERS: ${{ vars.MAINTAINERS }}

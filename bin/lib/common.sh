@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Functions shared by the scripts in bin/. Source this file. It needs only bash 3.2 and standard Unix tools.
+# Functions shared by the scripts in bin/ and scripts/. Source this file. It needs only bash 3.2 and standard Unix tools.
 # Without the argument --keep-environment, it also adjusts the variables for JVMs and proxies.
 
 # The oldest Java version that can run the service.

@@ -1,4 +1,4 @@
-// Paths are relative to the repository's root, from which bin/test-console runs ESLint.
+// Paths are relative to the repository's root, from which scripts/test-console runs ESLint.
 import js from '@eslint/js';
 import globals from 'globals';
 

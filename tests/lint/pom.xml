@@ -10,7 +10,7 @@
   </parent>
   <artifactId>canvass-lint</artifactId>
   <name>Canvass lint</name>
-  <description>Runs Error Prone and NullAway for bin/lint.</description>
+  <description>Runs Error Prone and NullAway for scripts/lint.</description>
 
   <properties>
     <!-- This module is not published. -->

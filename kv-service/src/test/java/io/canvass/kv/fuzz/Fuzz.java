@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The main class of {@code bin/fuzz}. Fuzzes the nodes' HTTP, peer and etcd ports in turn until time is up. On a failure, it
+ * The main class of {@code scripts/fuzz}. Fuzzes the nodes' HTTP, peer and etcd ports in turn until time is up. On a failure, it
  * prints how to reproduce it and exits with status 1.
  */
 public final class Fuzz {
@@ -104,7 +104,7 @@ public final class Fuzz {
             long number = numbers.nextLong();
             Optional<String> fault = node.http().next(number);
             if (fault.isPresent()) {
-                return fault.map(what -> what + "\nAlone again: bin/fuzz --only http:" + number);
+                return fault.map(what -> what + "\nAlone again: scripts/fuzz --only http:" + number);
             }
         }
         Plain.endLeases(node.httpPort());
@@ -114,7 +114,7 @@ public final class Fuzz {
             Optional<String> fault = peer.next(number);
             peerConnections++;
             if (fault.isPresent()) {
-                return fault.map(what -> what + "\nAfter the peer connection: bin/fuzz --only peer:" + number
+                return fault.map(what -> what + "\nAfter the peer connection: scripts/fuzz --only peer:" + number
                         + ", or one of the twenty before it");
             }
         }
@@ -128,7 +128,7 @@ public final class Fuzz {
             long number = numbers.nextLong();
             Optional<String> fault = etcd.next(number);
             if (fault.isPresent()) {
-                return fault.map(what -> what + "\nAlone again: bin/fuzz --only etcd:" + number);
+                return fault.map(what -> what + "\nAlone again: scripts/fuzz --only etcd:" + number);
             }
         }
         // An expiry would change the revision during the other turns.

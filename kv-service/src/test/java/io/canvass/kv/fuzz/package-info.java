@@ -1,6 +1,6 @@
 /**
  * Sends valid, corrupted and random data to a node's HTTP and peer ports, and checks invariants. Each connection has
- * its own seed, so it can be replayed alone. {@code bin/fuzz} runs this package on the node's class path, without a
+ * its own seed, so it can be replayed alone. {@code scripts/fuzz} runs this package on the node's class path, without a
  * test framework.
  */
 @NullMarked

@@ -71,7 +71,7 @@ class ExplorationOfFaultsTest {
         assertThat(found.getFirst()).isEqualTo("caught");
         assertThat(found.get(1)).startsWith(invariant + " after ");
 
-        List<String> told = new ArrayList<>(List.of("bin/explore " + world + ": " + found.get(1), ""));
+        List<String> told = new ArrayList<>(List.of("scripts/explore " + world + ": " + found.get(1), ""));
         told.addAll(found.subList(2, found.size()));
         String printed = String.join("\n", told) + "\n";
         Path kept = FOLDER.resolve(fault + ".txt");

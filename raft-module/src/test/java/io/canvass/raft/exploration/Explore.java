@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** {@code bin/explore}: explores one model and prints a report, or replays one path. */
+/** {@code scripts/explore}: explores one model and prints a report, or replays one path. */
 public final class Explore {
     private static final String SHOW = "--show";
 
@@ -68,7 +68,7 @@ public final class Explore {
         Report report = exploration.run();
         double seconds = (System.nanoTime() - start) / 1e9;
         long used = memoryOf(exploration);
-        System.out.println("bin/explore " + bounds + "\n");
+        System.out.println("scripts/explore " + bounds + "\n");
         report.lines().forEach(System.out::println);
         System.out.printf(Locale.ROOT,
                 "%.0f s, %.0f states a second, %d MB in use at the end, of at most %d%n", seconds,

@@ -8,7 +8,7 @@ import io.canvass.raft.planted.Finding;
 
 /**
  * Explores the variant of the core that loaded this class (see {@code io.canvass.raft.planted.Variant#ask}). Takes the
- * options of {@code bin/explore} and returns a {@link Finding}, with the path to any violation.
+ * options of {@code scripts/explore} and returns a {@link Finding}, with the path to any violation.
  */
 public final class FirstFinding implements Function<List<String>, List<String>> {
     /** Public because {@code Variant} calls it by reflection. */
@@ -26,7 +26,7 @@ public final class FirstFinding implements Function<List<String>, List<String>> 
                 Finding.caught(finding.broken().invariant() + " after " + report.depth() + " choices").lines());
         lines.addAll(finding.walk().lines());
         lines.add("");
-        lines.add("bin/explore " + String.join(" ", options) + " --show \"" + finding.walk().path() + "\"");
+        lines.add("scripts/explore " + String.join(" ", options) + " --show \"" + finding.walk().path() + "\"");
         return lines;
     }
 }

@@ -56,7 +56,7 @@ class PlantedFaultFilesTest {
         String table = Files.readString(Path.of("src/test/resources/planted-faults.md"));
         List<String> rows = table.lines().filter(line -> line.startsWith("| [")).toList();
 
-        assertThat(rows).as("bin/planted-faults regenerates the table").hasSameSizeAs(faults());
+        assertThat(rows).as("scripts/planted-faults regenerates the table").hasSameSizeAs(faults());
         for (int i = 0; i < rows.size(); i++) {
             assertThat(rows.get(i)).startsWith(FaultTable.beginningOf(faults().get(i)));
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** {@code bin/planted-faults}: runs every check on every fault, and writes a file per finding and a table. */
+/** {@code scripts/planted-faults}: runs every check on every fault, and writes a file per finding and a table. */
 public final class PlantedFaults {
     /** Exit status after a check hangs. Its thread cannot be stopped, so a new process must continue. */
     private static final int GO_ON = 3;
@@ -83,7 +83,7 @@ public final class PlantedFaults {
             for (Check check : Check.ALL) {
                 if (check.concerns(fault) && !found.containsKey(check)) {
                     throw new PlantedFaultException("The " + check.heading() + " were not run on " + fault
-                            + ": run bin/planted-faults without names");
+                            + ": run scripts/planted-faults without names");
                 }
             }
             if (found.values().stream().noneMatch(Finding::caught)) {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 import io.canvass.raft.core.RoundSummary;
 
-/** {@code bin/simulate --core}: performs random runs up to a count or time limit, and prints a coverage table. */
+/** {@code scripts/simulate --core}: performs random runs up to a count or time limit, and prints a coverage table. */
 public final class Simulate {
     /** With at least this many runs, every kind of fault and rare situation must occur. */
     private static final long MUST_MEET_ALL = 300;
@@ -81,7 +81,7 @@ public final class Simulate {
             } catch (AssertionError e) {
                 System.out.println(e.getMessage() + "\n" + e.getCause());
                 String nodes = size == RunOptions.ANY_SIZE ? "" : " --nodes " + size;
-                System.out.println("bin/simulate --core --seed " + seed + nodes + " prints the full trace; add --shrink for a"
+                System.out.println("scripts/simulate --core --seed " + seed + nodes + " prints the full trace; add --shrink for a"
                         + " smaller run");
                 return false;
             }

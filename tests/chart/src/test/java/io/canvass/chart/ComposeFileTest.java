@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks docker-compose.yml for constructs that fail on some engines. bin/test-compose runs it on a real engine. */
+/** Checks docker-compose.yml for constructs that fail on some engines. scripts/test-compose runs it on a real engine. */
 @Tag("full")
 class ComposeFileTest {
     private final Map<String, Map<String, Object>> services = services();

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 import io.canvass.raft.simulation.InvariantViolation;
 
-/** {@code bin/simulate}: runs seeds of the whole node, and prints what they reached. Also checks the injected faults. */
+/** {@code scripts/simulate}: runs seeds of the whole node, and prints what they reached. Also checks the injected faults. */
 public final class NodeRuns implements Function<List<String>, List<String>> {
     private static final int LAST_LINES = 60;
     private static final int SEEDS_PER_LINE = 50;
@@ -54,7 +54,7 @@ public final class NodeRuns implements Function<List<String>, List<String>> {
         report.violation().ifPresent(violation -> {
             List<String> trace = run(seed, days, true).trace();
             throw new AssertionError(String.join("\n", trace.subList(Math.max(0, trace.size() - LAST_LINES), trace.size()))
-                    + "\nReplay it with bin/simulate --seed " + seed + (days == 0 ? "" : " --days " + days), violation);
+                    + "\nReplay it with scripts/simulate --seed " + seed + (days == 0 ? "" : " --days " + days), violation);
         });
         return report;
     }

@@ -15,7 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The heap contains tokens and values, so no shipped configuration may dump or expose it. */
 class NoHeapDumpsTest {
-    private static final List<String> SHIPPED = List.of("bin", "distribution", "docker", "helm", "Dockerfile", "docker-compose.yml");
+    private static final List<String> SHIPPED =
+            List.of("bin", "scripts", "distribution", "docker", "helm", "Dockerfile", "docker-compose.yml");
     private static final List<String> ENDPOINTS_THAT_TELL = List.of("heapdump", "env", "configprops", "threaddump", "*");
 
     private static Path root() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Fuzzes the HTTP, peer and etcd ports of a real node. {@code bin/fuzz} runs the same checks for longer. */
+/** Fuzzes the HTTP, peer and etcd ports of a real node. {@code scripts/fuzz} runs the same checks for longer. */
 @Timeout(300)
 @Tag("long")
 class FuzzIT {

@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs sections of the manual as they are written, on hosts with a real systemd. The scenarios in {@code hosts} name
  * the sections, and put faults and checks between them.
  *
- * <p>The hosts need all rights of root, which CI takes from the other tests. So {@code bin/test-hosts} runs this class
+ * <p>The hosts need all rights of root, which CI takes from the other tests. So {@code scripts/test-hosts} runs this class
  * by its name.
  */
 @Timeout(3600)
@@ -71,7 +71,7 @@ class InstalledCluster {
             document.append(SECTION.matcher(read(SecuredClusterIT.HOSTS.resolve(scenario)))
                     .replaceAll(found -> Matcher.quoteReplacement(section(found.group(1), found.group(2)))));
         }
-        Shell.Result root = Shell.run(Repository.root(), LIMIT, List.of("bin/lib/host-root"));
+        Shell.Result root = Shell.run(Repository.root(), LIMIT, List.of("scripts/lib/host-root"));
         assertThat(root.exitValue()).as("%s", root).isZero();
         SecuredClusterIT.provideArchive(folder);
         List<String> shell =

@@ -29,7 +29,8 @@ class PortabilityTest {
     @Test
     void noAotCacheIsUsedWithMachineCode() throws IOException {
         Map<String, String> users = files(
-                "Dockerfile", "bin", "distribution", "docker", "docs", "helm", "kv-service/src/main/java/io/canvass/kv/aot", "test-support/src/main");
+                "Dockerfile", "bin", "scripts", "distribution", "docker", "docs", "helm",
+                "kv-service/src/main/java/io/canvass/kv/aot", "test-support/src/main");
         users.values().removeIf(text -> !text.contains("-XX:AOTCache"));
         assertThat(users).containsKeys("bin/cluster", "distribution/bin/canvass");
         users.forEach((name, text) ->
@@ -39,7 +40,7 @@ class PortabilityTest {
 
     @Test
     void theFlagsOfANodeStandInOneFile() throws IOException {
-        Map<String, String> copies = files("Dockerfile", "bin", "distribution", "docker", "docs", "helm",
+        Map<String, String> copies = files("Dockerfile", "bin", "scripts", "distribution", "docker", "docs", "helm",
                 "kv-store/src/main/java", "kv-node/src/main/java", "kvctl/src/main/java", "kv-service/src/main/java");
         copies.values().removeIf(text -> !text.contains("MaxInlineLevel=8") && !text.contains("ProfileDelayFactor"));
         assertThat(copies.keySet()).containsExactly("distribution/jvm.options");
@@ -91,8 +92,8 @@ class PortabilityTest {
 
     @Test
     void noScriptNeedsGnuTools() throws IOException {
-        Map<String, String> scripts = files("bin");
-        assertThat(scripts).containsKey("bin/release");
+        Map<String, String> scripts = files("bin", "scripts");
+        assertThat(scripts).containsKey("scripts/release");
         // The Kubernetes test and the build of the archive run only on Linux.
         scripts.keySet().removeIf(name -> name.contains("kubernetes") || name.equals("bin/archive"));
         scripts.forEach((name, text) -> assertThat(text.lines().filter(GNU_ONLY.asPredicate())).as(name).isEmpty());

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Bad input stops {@code bin/release} before it builds anything. {@code bin/test-release} tests a whole release. */
+/** Bad input stops {@code scripts/release} before it builds anything. {@code bin/test-release} tests a whole release. */
 @Tag("full")
 class ReleaseScriptTest {
     @TempDir
@@ -32,9 +32,9 @@ class ReleaseScriptTest {
     @BeforeEach
     void commitTheScripts() throws IOException {
         Files.writeString(checkout.resolve("CHANGELOG.md"), "## 1.0.0\n## 1.0.1-rc.1\n");
-        String commit = "cp -R \"$0\" . && git init -q && git add ."
+        String commit = "cp -R \"$0/bin\" \"$0/scripts\" . && git init -q && git add ."
                 + " && git -c user.name=a -c user.email=a@b commit -qm a";
-        Shell.Result result = run(List.of("sh", "-c", commit, Repository.root().resolve("bin").toString()));
+        Shell.Result result = run(List.of("sh", "-c", commit, Repository.root().toString()));
         assertThat(result.exitValue()).as("%s", result).isZero();
     }
 
@@ -68,8 +68,8 @@ class ReleaseScriptTest {
     @Test
     void aReleaseIsUnsignedOnlyOnRequestAndWithoutTests() {
         assertRefused(2, "either --key or --unsigned", "1.0.0", "--unsigned", "--without-tests");
-        assertThat(run(List.of("bin/release", "1.0.0")).err()).contains("--key is missing");
-        assertThat(run(List.of("bin/release", "1.0.0", "--unsigned", "--url", "https://example.net", "--image", "a",
+        assertThat(run(List.of("scripts/release", "1.0.0")).err()).contains("--key is missing");
+        assertThat(run(List.of("scripts/release", "1.0.0", "--unsigned", "--url", "https://example.net", "--image", "a",
                 "--maintainer", "A <a@example.net>")).err()).contains("the tests need the signatures");
     }
 
@@ -92,7 +92,7 @@ class ReleaseScriptTest {
     }
 
     private void assertRefused(int status, String message, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("bin/release", "--key", "a@example.net", "--url",
+        List<String> command = new ArrayList<>(List.of("scripts/release", "--key", "a@example.net", "--url",
                 "https://example.net", "--image", "example.net:5000/a/b", "--maintainer", "Ä & B <a@example.net>"));
         command.addAll(List.of(arguments));
         Shell.Result result = run(command);

@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** {@code bin/check --repeat} in a small repository, with a stand-in for Maven. */
+/** {@code scripts/check --repeat} in a small repository, with a stand-in for Maven. */
 @Tag("full")
 class RepeatScriptTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String REPOSITORY = """
-            mkdir -p bin tools m/src/test/java/p m/target/surefire-reports
-            cp -R "$1/bin/check" "$1/bin/lib" bin/
+            mkdir -p tools m/src/test/java/p m/target/surefire-reports
+            cp -R "$1/bin" "$1/scripts" .
             ln -s "$1/.ci" .ci
             cd m/src/test/java/p
             echo 'class OldTest {}' >OldTest.java
@@ -108,7 +108,7 @@ class RepeatScriptTest {
     }
 
     private Shell.Result repeat(String variables, String arguments) {
-        String command = variables + " PATH=$PWD/tools:$PATH bin/check --repeat --no-build " + arguments;
+        String command = variables + " PATH=$PWD/tools:$PATH scripts/check --repeat --no-build " + arguments;
         return Shell.run(folder, PATIENCE, List.of("bash", "-c", command));
     }
 

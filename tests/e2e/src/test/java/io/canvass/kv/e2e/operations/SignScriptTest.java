@@ -21,16 +21,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Runs {@code .github/sign} with a throw-away key, on folders like those of {@code bin/release --unsigned}. */
+/** Runs {@code .github/sign} with a throw-away key, on folders like those of {@code scripts/release --unsigned}. */
 @Tag("full")
 class SignScriptTest {
     private static final String LIBRARY = "io/canvass/canvass-raft/1.0.0/canvass-raft-1.0.0";
 
     private static final String BUILD = """
             mkdir -m 700 owner user tmp
-            mkdir -p checkout/.github checkout/bin
+            mkdir -p checkout/.github
             cp "$0/.github/sign" checkout/.github
-            cp -R "$0/bin/lib" checkout/bin
+            cp -R "$0/bin" "$0/scripts" checkout
             git -C checkout init -q
             git -C checkout -c user.name=a -c user.email=a@b commit -qm a --allow-empty
             owner() { gpg --homedir owner -q --batch --pinentry-mode loopback --passphrase "$PASSPHRASE" "$@"; }

@@ -133,7 +133,7 @@ class WorkflowsTest {
 
     @Test
     void noRuleHidesAnAdvisoryInTheNettyOfTheEtcdPort() throws IOException {
-        String sbom = Files.readString(Repository.root().resolve("bin/lib/release/embedded-libraries.jq"));
+        String sbom = Files.readString(Repository.root().resolve("scripts/lib/release/embedded-libraries.jq"));
         for (JsonNode rule : read(GITHUB.resolve("grype.yaml")).path("ignore")) {
             assertThat(rule.path("vulnerability").asString()).as("%s", rule).isNotBlank();
             assertThat(rule.path("reason").asString()).as("%s", rule).isNotBlank();

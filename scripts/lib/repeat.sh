@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# bin/check --repeat. Source this file after bin/lib/common.sh, in the repository's root.
+# scripts/check --repeat. Source this file after bin/lib/common.sh, in the repository's root.
 
 # shellcheck source=.ci/report.sh
 . .ci/report.sh

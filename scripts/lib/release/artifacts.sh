@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Builds the artifacts of bin/release from SOURCE into STAGE.
+# Builds the artifacts of scripts/release from SOURCE into STAGE.
 
 readonly JAR=kv-service/target/canvass-kv-service.jar
 readonly JAR_SBOM=kv-service/target/classes/META-INF/sbom/application.cdx.json
@@ -71,6 +71,6 @@ complete_sboms() {
     netty=$(netty_version) || fail "gRPC's jar does not name its version of Netty, which the SBOMs need"
     for file in "$STAGE"/*.cdx.json; do
         edit "$file" jq --slurpfile jar "$SOURCE/$JAR_SBOM" --arg netty "$netty" \
-            --from-file "$SOURCE/bin/lib/release/embedded-libraries.jq"
+            --from-file "$SOURCE/scripts/lib/release/embedded-libraries.jq"
     done
 }

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The client of bin/test-kubernetes. It runs in a pod. Each key's value is its name.
+ * The client of scripts/test-kubernetes. It runs in a pod. Each key's value is its name.
  *
  * <pre>
  * write SCHEME HOST PREFIX   writes until /tmp/stop exists, and prints "ok KEY MILLIS" or "failed KEY REASON"

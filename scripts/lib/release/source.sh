@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Makes the copy of the repository from which bin/release builds, with the release's version, addresses and maintainers.
+# Makes the copy of the repository from which scripts/release builds, with the release's version, addresses and maintainers.
 
 as_xml() { sed 's/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g' <<<"$1"; }
 as_yaml() { jq -n --arg text "$1" '$text'; }

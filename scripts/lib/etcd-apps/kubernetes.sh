@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The scenarios on the one-node Kubernetes. The API server reaches the secured cluster with a client certificate.
 
-readonly APISERVER=$ROOT/bin/lib/kubernetes/apiserver KILLS=10
+readonly APISERVER=$ROOT/scripts/lib/kubernetes/apiserver KILLS=10
 # Both are a fifteenth of their defaults. A watch that resumes needs progress that is newer than the last compaction.
 readonly COMPACTION=--etcd-compaction-interval=20s PROGRESS=--kv.watch.progress-interval=1s
 
