@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The output of {@code kvctl snapshot verify}, {@code restore} and {@code recover}. */
@@ -156,7 +157,7 @@ class OfflineCommandsTest {
         List<String> settings = Stream.of(KvProperties.S3.class.getRecordComponents())
                 .map(setting -> "--s3-" + DataObjectPropertyName.toDashedForm(setting.getName()))
                 .toList();
-        assertThat(Kvctl.commands().getSubcommands().get("restore").getCommandSpec().optionsMap().keySet())
+        assertThat(requireNonNull(Kvctl.commands().getSubcommands().get("restore")).getCommandSpec().optionsMap().keySet())
                 .filteredOn(option -> option.startsWith("--s3-"))
                 .isNotEmpty()
                 .isSubsetOf(settings);
