@@ -96,7 +96,6 @@ enum Merge {
         table.put("Progress.earlierTripNanos", ZERO);
         table.put("ProposalGate.timedIndex", ZERO);
         table.put("ProposalGate.appendedNanos", ZERO);
-        table.put("ProposalGate.syncedNanos", ZERO);
         table.put("ProposalGate.score", ZERO);
         table.put("Progress.session", SESSION);
         table.put("Progress.matchedNanos", PAST);
