@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -111,8 +112,13 @@ final class Faults {
         });
     }
 
-    private void strike(Kind kind) {
-        SimulatedReplica victim = victim();
+    private void strike(Kind drawn) {
+        // The installation of a snapshot is so short that a random crash would hardly ever hit one.
+        Optional<SimulatedReplica> installing = simulation.replicas().stream()
+                .filter(replica -> replica.isUp() && replica.disk().isInstalling() && kinds.contains(Kind.CRASH))
+                .findFirst();
+        Kind kind = installing.isPresent() ? Kind.CRASH : drawn;
+        SimulatedReplica victim = installing.orElseGet(this::victim);
         int other = random.nextInt(simulation.options().servers());
         if (simulation.trace().isOn()) {
             simulation.trace().add("", "! " + (strikes - 1) + " " + kind + " " + victim.key().nodeId() + " n" + other);
