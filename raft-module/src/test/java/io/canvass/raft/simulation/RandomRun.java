@@ -157,7 +157,7 @@ final class RandomRun {
         SimulatedReplica through = null;
         long life = 0;
         long deadline = end + HEALED_WITHIN_NANOS;
-        long applied = 0;
+        long moved = 0;
         while (written == null || !simulation.clients().isAcknowledged(written.index()) || !areEqual(written)) {
             if (simulation.now() >= deadline) {
                 throw new InvariantViolation(
@@ -166,8 +166,8 @@ final class RandomRun {
             SimulatedReplica leader = simulation.leader();
             // A steady load can leave more entries than small appends carry in that time. They must keep moving.
             if (options.pace().hasSteadyLoad() && committedAfterNanos == 0 && leader != null && leader == through
-                    && leader.applied() > applied) {
-                applied = leader.applied();
+                    && written != null && progress(leader, written) > moved) {
+                moved = progress(leader, written);
                 deadline = Math.max(deadline, simulation.now() + 2 * RunOptions.TIMEOUT_NANOS);
             }
             // The previous leader may never learn the outcome, because it may have been removed or restarted.
@@ -183,6 +183,12 @@ final class RandomRun {
             }
         }
         healedAfterNanos = simulation.now() - end;
+    }
+
+    /** Counts replicated entries too, because a backlog from an earlier epoch commits only as a whole. */
+    private static long progress(SimulatedReplica leader, Entry written) {
+        return leader.applied()
+                + leader.core().status().peers().stream().mapToLong(peer -> Math.min(peer.matchIndex(), written.index())).sum();
     }
 
     private boolean areEqual(Entry written) {
