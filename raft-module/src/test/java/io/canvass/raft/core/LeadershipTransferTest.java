@@ -1,6 +1,7 @@
 package io.canvass.raft.core;
 
 import java.util.List;
+import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,16 +235,16 @@ class LeadershipTransferTest {
     @Test
     void noProposalIsHeldDuringATransfer() {
         CoreFixture replica = leader();
-        for (long index = 5; index <= 7; index++) {
+        for (long index = 8; index <= 16; index += 4) {
             long sentAt = replica.now();
-            replica.propose(index, "x");
+            LongStream.rangeClosed(index - 3, index).forEach(request -> replica.propose(request, "x"));
             replica.at(sentAt + 10).persisted();
             replica.response(N2, follows(1, sentAt, index));
         }
-        replica.propose(8, "x");
+        replica.propose(17, "x");
         assertThat(replica.core.holdProposalsUntil(1)).isEqualTo(replica.now() + HEARTBEAT);
 
-        replica.handOver(9, N2, PATIENCE);
+        replica.handOver(18, N2, PATIENCE);
 
         assertThat(replica.core.holdProposalsUntil(1)).isZero();
     }

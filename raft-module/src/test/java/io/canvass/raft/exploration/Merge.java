@@ -95,6 +95,7 @@ enum Merge {
         table.put("Progress.tripNanos", ZERO);
         table.put("Progress.earlierTripNanos", ZERO);
         table.put("ProposalGate.timedIndex", ZERO);
+        table.put("ProposalGate.proposals", ZERO);
         table.put("ProposalGate.appendedNanos", ZERO);
         table.put("ProposalGate.score", ZERO);
         table.put("Progress.session", SESSION);

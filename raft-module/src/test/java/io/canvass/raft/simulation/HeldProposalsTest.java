@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.canvass.raft.core.Bytes;
@@ -79,6 +80,32 @@ class HeldProposalsTest {
         assertThat(call(1, 20).getMax()).isLessThan(NEAR_NANOS + SYNC_NANOS + SLACK_NANOS);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, false", "4, true", "50, true"})
+    void proposalsAreHeldOnlyWhileSeveralShareACommit(int proposals, boolean held) {
+        bursts(5, proposals);
+
+        assertThat(holds()).isEqualTo(held);
+    }
+
+    @Test
+    void theHoldingEndsWhenTheLoadFalls() {
+        closeTheGate();
+        bursts(2, 1);
+
+        assertThat(holds()).isFalse();
+    }
+
+    /** The leader still remembers the short round trips. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void fewCallersWaitForOneRoundTripOnLinksThatHaveJustBecomeLong(int callers) {
+        bursts(5, callers);
+        followers.forEach(follower -> tripNanos[follower.number()] = FAR_NANOS);
+
+        assertThat(call(callers, 12).getMax()).isLessThan(FAR_NANOS + 2 * SYNC_NANOS + SLACK_NANOS);
+    }
+
     /** Without a hold, a write waits only for the sync in progress, for its own, and for one round trip. */
     @ParameterizedTest
     @CsvSource({"20000, 100", "20000, 1000", "20000, 10000", "80000, 1000", "2000, 1000"})
@@ -94,7 +121,7 @@ class HeldProposalsTest {
     void proposalsAreHeldBetweenZonesOnlyWhileCommitsTakeLonger(int followerSyncs, boolean held) {
         place(SYNC_NANOS, SYNC_NANOS);
         followers.forEach(follower -> follower.disk().everySyncTakes(followerSyncs * SYNC_NANOS));
-        call(1, 5);
+        bursts(5, 8);
 
         assertThat(holds()).isEqualTo(held);
     }
@@ -113,7 +140,7 @@ class HeldProposalsTest {
     @CsvSource({"4900, true", "5100, false"})
     void slowCommitsHoldProposalsOnlyUpToARoundTripOfFiveMilliseconds(long tripMicros, boolean held) {
         place(tripMicros * MICRO, 20 * MILLI);
-        call(1, 5);
+        bursts(5, 8);
 
         assertThat(holds()).isEqualTo(held);
     }
@@ -122,7 +149,7 @@ class HeldProposalsTest {
     void oneSlowSyncBetweenRegionsHoldsNothing() {
         place(FAR_NANOS, SYNC_NANOS);
         simulation.replicas().forEach(replica -> replica.disk().stallUntil(simulation.now() + 3 * FAR_NANOS));
-        call(1, 1);
+        bursts(1, 8);
 
         assertThat(holds()).isFalse();
     }
@@ -131,7 +158,7 @@ class HeldProposalsTest {
     void oneLateCommitDoesNotEndTheHolding() {
         closeTheGate();
         followers.forEach(follower -> follower.disk().stallUntil(simulation.now() + T / 5));
-        call(1, 1);
+        bursts(1, 8);
 
         assertThat(holds()).isTrue();
     }
@@ -140,7 +167,7 @@ class HeldProposalsTest {
     void theHoldingEndsWhenTheLinksBecomeLong() {
         closeTheGate();
         place(FAR_NANOS, SYNC_NANOS);
-        call(1, 2);
+        bursts(2, 8);
 
         assertThat(holds()).isFalse();
     }
@@ -151,7 +178,7 @@ class HeldProposalsTest {
         simulation.runFor(4 * T);
         closeTheGate();
         followers.getFirst().disk().everySyncTakes(T / 2);
-        call(1, 2);
+        bursts(2, 8);
 
         assertThat(call(16, 5).getMax()).isLessThan(FAR_NANOS + 2 * SYNC_NANOS + SLACK_NANOS);
     }
@@ -183,7 +210,7 @@ class HeldProposalsTest {
     void aSlowLeadersDiskIsNoReasonToHoldBetweenRegions() {
         place(FAR_NANOS, SYNC_NANOS);
         leader.disk().everySyncTakes(3 * FAR_NANOS);
-        call(1, 5);
+        bursts(5, 8);
 
         assertThat(holds()).isFalse();
     }
@@ -280,7 +307,16 @@ class HeldProposalsTest {
     }
 
     private void closeTheGate() {
-        call(1, 5);
+        bursts(5, 8);
+    }
+
+    /** The proposals of a burst arrive together, and are committed before the next burst. */
+    private void bursts(int bursts, int proposals) {
+        for (int burst = 0; burst < bursts; burst++) {
+            List<CompletableFuture<?>> writes = new ArrayList<>();
+            leader.ask(node -> IntStream.range(0, proposals).forEach(_ -> writes.add(node.propose(command(1)))));
+            assertThat(simulation.runUntil(() -> writes.stream().allMatch(CompletableFuture::isDone), 10 * T)).isTrue();
+        }
     }
 
     /** Whether the second of two proposals waits. */

@@ -1,6 +1,7 @@
 package io.canvass.kv.node.simulation;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -47,7 +48,8 @@ class HeldFenceTest {
         // The rounds begin half a tick apart, so in at least one of them the fence arrives during the hold.
         for (long phaseNanos : new long[] {0, TICK_NANOS / 2}) {
             for (int i = 0; i < 5; i++) {
-                assertThat(run.runUntil(put(follower)::isDone, T)).isTrue();
+                List<CompletableFuture<Result>> burst = IntStream.range(0, 8).mapToObj(_ -> put(follower)).toList();
+                assertThat(run.runUntil(burst.getLast()::isDone, T)).isTrue();
             }
             runFor(T - run.now() % TICK_NANOS + phaseNanos);
             long revision = leader.store.revision();
