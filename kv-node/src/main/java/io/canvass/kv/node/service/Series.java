@@ -72,13 +72,17 @@ public final class Series implements AutoCloseable {
     }
 
     /**
-     * Runs an unconditional write whose result the caller does not need.
-     *
-     * @return only the revision, if an earlier attempt ran and its result is no longer stored
+     * Starts an unconditional write. Its result has only the revision if an earlier attempt ran, and that attempt's
+     * result is no longer stored.
      */
-    public Result run(long number, Command command) {
+    public Pending<Result> beginUnconditional(long number, Command command) {
+        Pending<Result> write = begin(number, command, Repeat.SAFE);
+        return new Pending<>(write.done(), () -> evenIfDiscarded(write));
+    }
+
+    private static Result evenIfDiscarded(Pending<Result> write) {
         try {
-            return begin(number, command, Repeat.SAFE).get();
+            return write.get();
         } catch (Refusal e) {
             if (e.kind() == Kind.RESULT_DISCARDED && e.facts().get("revision") instanceof Long revision) {
                 return Result.newBuilder().setRevision(revision).setReplayed(true).build();

@@ -14,6 +14,7 @@ import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.node.config.KvProperties;
+import io.canvass.kv.node.service.Pending;
 import io.canvass.kv.node.service.Series;
 import io.canvass.kv.node.service.Writes;
 import io.canvass.kv.store.model.ShedLockKeys;
@@ -24,8 +25,8 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 
 /**
- * Runs one import. It groups entries into transactions and writes them in order, with one transaction in memory at a time.
- * Not thread-safe.
+ * Runs one import. It groups entries into transactions, and reads each transaction while the previous one is written. Only one
+ * is in flight, so nothing is written after a failure. Not thread-safe.
  */
 final class ImportRun {
     private static final List<String> MEMBERS = List.of("key", "key64", "value", "value64", "revision", "createRevision",
@@ -47,8 +48,10 @@ final class ImportRun {
     /** The first and last line numbers of the current transaction. */
     private long chunkStart;
     private long chunkEnd;
-    /** The first line of the transaction being written, or 0. */
+    private Optional<Sent> sent = Optional.empty();
+    /** The first and last line numbers of the transaction being written, or 0. */
     private long unwritten;
+    private long unwrittenEnd;
     private long read;
     private long imported;
     private long leased;
@@ -61,6 +64,9 @@ final class ImportRun {
         WRITE_WITHOUT_LEASE,
         SKIP
     }
+
+    /** @param leased the import's count when this transaction was complete */
+    private record Sent(Pending<Result> result, int entries, long bytes, long leased) {}
 
     ImportRun(Writes writes, KvProperties settings, Series series, NdjsonLines lines, LeasedKeys leasedKeys) {
         this.writes = writes;
@@ -92,22 +98,36 @@ final class ImportRun {
 
     /** Where the import stopped, worded as the start of an error message. */
     String place() {
-        return unwritten > 0 && unwritten < chunkEnd
-                ? "In lines " + unwritten + " to " + chunkEnd
+        return unwritten > 0 && unwritten < unwrittenEnd
+                ? "In lines " + unwritten + " to " + unwrittenEnd
                 : "At line " + line();
     }
 
     /** @throws ProblemException if a line is invalid or a transaction fails */
     void run() throws IOException {
         // A retry must form the same transactions, so none is written early.
-        lines.keeping(() -> chunkBytes, () -> {});
-        for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
-            take(line.get());
+        lines.keeping(this::keptBytes, this::awaitSent);
+        lines.beforeReading(() -> {
+            if (lines.waits()) {
+                awaitSent();
+            }
+        });
+        try {
+            for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
+                take(line.get());
+            }
+            if (headed && !ended) {
+                throw QueryParameters.invalid("The export was cut short: its last line is missing.");
+            }
+            send();
+        } finally {
+            // A failure of this transaction replaces that of a later line.
+            awaitSent();
         }
-        if (headed && !ended) {
-            throw QueryParameters.invalid("The export was cut short: its last line is missing.");
-        }
-        write();
+    }
+
+    private long keptBytes() {
+        return chunkBytes + sent.map(Sent::bytes).orElse(0L);
     }
 
     /** A parsed line: an entry, or the header or trailer of an export. */
@@ -190,7 +210,10 @@ final class ImportRun {
         if (chunk.getThenCount() == settings.txn().maxOps()
                 || chunkBytes + bytes > settings.request().maxSize().toBytes()
                 || keys.contains(put.getKey())) {
-            write();
+            send();
+        }
+        if (keptBytes() + bytes > settings.request().maxSize().toBytes()) {
+            awaitSent();
         }
         if (keys.isEmpty()) {
             chunkStart = lines.number();
@@ -201,23 +224,37 @@ final class ImportRun {
         chunk.addThen(Operation.newBuilder().setPut(put));
     }
 
-    private void write() {
+    private void send() {
+        awaitSent();
         int entries = chunk.getThenCount();
         if (entries == 0) {
             return;
         }
         Command command = Command.newBuilder().setTxn(chunk).build();
+        unwritten = chunkStart;
+        unwrittenEnd = chunkEnd;
+        sent = Optional.of(new Sent(series.beginUnconditional(++chunks, command), entries, chunkBytes, leased));
         chunk = Txn.newBuilder();
         chunkBytes = 0;
         keys.clear();
-        chunks++;
-        unwritten = chunkStart;
-        Result result = series.run(chunks, command);
+    }
+
+    private void awaitSent() {
+        if (sent.isEmpty()) {
+            return;
+        }
+        Sent write = sent.get();
+        sent = Optional.empty();
+        // After a failure, the lines that were read ahead do not count.
+        long leasedSoFar = leased;
+        leased = write.leased();
+        Result result = write.result().get();
         if (result.hasRefused()) {
             throw WriteRefusals.of(result.getRefused());
         }
+        leased = leasedSoFar;
         unwritten = 0;
-        imported += entries;
+        imported += write.entries();
         revision = result.getRevision();
     }
 }
