@@ -17,7 +17,10 @@ final class Rows {
 
     private Rows() {}
 
-    /** The other rows need the keys of the first. The cold rows precede the warm-ups, and the faults come last. */
+    /**
+     * The other rows need the keys of the first. The cold rows precede the warm-ups, the memory is measured before the large
+     * requests, and the faults come last.
+     */
     static List<Row> all(Floor floor, String tool, int pairs) {
         double read = floor.millis(1, 0);
         double write = floor.millis(1, 1);
@@ -81,17 +84,17 @@ final class Rows {
                         .asShareOf(warmWrites),
                 rate("rest-reads", "REST reads, 64 callers", reads, restReads, restReads),
                 rate("rest-writes", "REST writes, 64 callers", writes, restWrites, restWrites),
-                rate("java-reads", "The Java client's reads, 64 callers", reads, javaReads, javaReads),
-                rate("java-writes", "The Java client's writes, 64 callers", writes, javaWrites, javaWrites),
-                rate("txns", "Transactions, 64 callers", writes, transactions, transactions),
-                rate("large-reads", "Reads of 64 kB, 64 callers", reads, Workloads::largeReads, READS),
-                rate("large-writes", "Writes of 64 kB, 64 callers", writes,
-                        Workloads.fullLoad(store -> store.calls()::putLarge), WRITES),
-                time("import", "An import of 10,000 keys", Double.NaN, imports, transactions),
                 time("page", "A page of 500 keys under writes", read, SizeRuns::pages, FAST_READS, FAST_WRITES),
                 new Row("memory", "Memory of a node under load", Row.Unit.MEGABYTES, Double.NaN, Workloads.memory(),
                         WRITES),
                 new Row("disk", "Disk space of a node", Row.Unit.MEGABYTES, Double.NaN, SizeRuns.disk()),
+                rate("java-reads", "The Java client's reads, 64 callers", reads, javaReads, javaReads),
+                rate("java-writes", "The Java client's writes, 64 callers", writes, javaWrites, javaWrites),
+                rate("txns", "Transactions, 64 callers", writes, transactions, transactions),
+                time("import", "An import of 10,000 keys", Double.NaN, imports, transactions),
+                rate("large-reads", "Reads of 64 kB, 64 callers", reads, Workloads::largeReads, READS),
+                rate("large-writes", "Writes of 64 kB, 64 callers", writes,
+                        Workloads.fullLoad(store -> store.calls()::putLarge), WRITES),
                 ofTool("tool-put", "etcd's tool: put", writes,
                         new EtcdTool(tool, "put", "--key-space-size=" + Keys.COUNT, "--val-size=" + Keys.VALUE_BYTES)),
                 ofTool("tool-range", "etcd's tool: range", reads, new EtcdTool(tool, "range", Keys.name(0).toStringUtf8())),
