@@ -108,7 +108,7 @@ final class ImportRun {
         // A retry must form the same transactions, so none is written early.
         lines.keeping(this::keptBytes, this::awaitSent);
         lines.beforeReading(() -> {
-            if (lines.waits()) {
+            if (sent.filter(write -> write.result().done().isDone()).isPresent()) {
                 awaitSent();
             }
         });
