@@ -72,17 +72,13 @@ public final class Series implements AutoCloseable {
     }
 
     /**
-     * Starts an unconditional write. Its result has only the revision if an earlier attempt ran, and that attempt's
-     * result is no longer stored.
+     * Runs an unconditional write whose result the caller does not need.
+     *
+     * @return only the revision, if an earlier attempt ran and its result is no longer stored
      */
-    public Pending<Result> beginUnconditional(long number, Command command) {
-        Pending<Result> write = begin(number, command, Repeat.SAFE);
-        return new Pending<>(write.done(), () -> evenIfDiscarded(write));
-    }
-
-    private static Result evenIfDiscarded(Pending<Result> write) {
+    public Result run(long number, Command command) {
         try {
-            return write.get();
+            return begin(number, command, Repeat.SAFE).get();
         } catch (Refusal e) {
             if (e.kind() == Kind.RESULT_DISCARDED && e.facts().get("revision") instanceof Long revision) {
                 return Result.newBuilder().setRevision(revision).setReplayed(true).build();

@@ -14,7 +14,6 @@ import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.node.config.KvProperties;
-import io.canvass.kv.node.service.Pending;
 import io.canvass.kv.node.service.Series;
 import io.canvass.kv.node.service.Writes;
 import io.canvass.kv.store.model.ShedLockKeys;
@@ -25,8 +24,8 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 
 /**
- * Runs one import. It groups entries into transactions, and reads each transaction while the previous one is written. Only one
- * is in flight, so nothing is written after a failure. Not thread-safe.
+ * Runs one import. It groups entries into transactions and writes them in order, with one transaction in memory at a time.
+ * Not thread-safe.
  */
 final class ImportRun {
     private static final List<String> MEMBERS = List.of("key", "key64", "value", "value64", "revision", "createRevision",
@@ -48,10 +47,8 @@ final class ImportRun {
     /** The first and last line numbers of the current transaction. */
     private long chunkStart;
     private long chunkEnd;
-    private Optional<Sent> sent = Optional.empty();
-    /** The first and last line numbers of the transaction being written, or 0. */
+    /** The first line of the transaction being written, or 0. */
     private long unwritten;
-    private long unwrittenEnd;
     private long read;
     private long imported;
     private long leased;
@@ -64,9 +61,6 @@ final class ImportRun {
         WRITE_WITHOUT_LEASE,
         SKIP
     }
-
-    /** @param leased the import's count when this transaction was complete */
-    private record Sent(Pending<Result> result, int entries, long bytes, long leased) {}
 
     ImportRun(Writes writes, KvProperties settings, Series series, NdjsonLines lines, LeasedKeys leasedKeys) {
         this.writes = writes;
@@ -98,36 +92,22 @@ final class ImportRun {
 
     /** Where the import stopped, worded as the start of an error message. */
     String place() {
-        return unwritten > 0 && unwritten < unwrittenEnd
-                ? "In lines " + unwritten + " to " + unwrittenEnd
+        return unwritten > 0 && unwritten < chunkEnd
+                ? "In lines " + unwritten + " to " + chunkEnd
                 : "At line " + line();
     }
 
     /** @throws ProblemException if a line is invalid or a transaction fails */
     void run() throws IOException {
         // A retry must form the same transactions, so none is written early.
-        lines.keeping(this::keptBytes, this::awaitSent);
-        lines.beforeReading(() -> {
-            if (sent.filter(write -> write.result().done().isDone()).isPresent()) {
-                awaitSent();
-            }
-        });
-        try {
-            for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
-                take(line.get());
-            }
-            if (headed && !ended) {
-                throw QueryParameters.invalid("The export was cut short: its last line is missing.");
-            }
-            send();
-        } finally {
-            // A failure of this transaction replaces that of a later line.
-            awaitSent();
+        lines.keeping(() -> chunkBytes, () -> {});
+        for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
+            take(line.get());
         }
-    }
-
-    private long keptBytes() {
-        return chunkBytes + sent.map(Sent::bytes).orElse(0L);
+        if (headed && !ended) {
+            throw QueryParameters.invalid("The export was cut short: its last line is missing.");
+        }
+        write();
     }
 
     /** A parsed line: an entry, or the header or trailer of an export. */
@@ -210,10 +190,7 @@ final class ImportRun {
         if (chunk.getThenCount() == settings.txn().maxOps()
                 || chunkBytes + bytes > settings.request().maxSize().toBytes()
                 || keys.contains(put.getKey())) {
-            send();
-        }
-        if (keptBytes() + bytes > settings.request().maxSize().toBytes()) {
-            awaitSent();
+            write();
         }
         if (keys.isEmpty()) {
             chunkStart = lines.number();
@@ -224,37 +201,23 @@ final class ImportRun {
         chunk.addThen(Operation.newBuilder().setPut(put));
     }
 
-    private void send() {
-        awaitSent();
+    private void write() {
         int entries = chunk.getThenCount();
         if (entries == 0) {
             return;
         }
         Command command = Command.newBuilder().setTxn(chunk).build();
-        unwritten = chunkStart;
-        unwrittenEnd = chunkEnd;
-        sent = Optional.of(new Sent(series.beginUnconditional(++chunks, command), entries, chunkBytes, leased));
         chunk = Txn.newBuilder();
         chunkBytes = 0;
         keys.clear();
-    }
-
-    private void awaitSent() {
-        if (sent.isEmpty()) {
-            return;
-        }
-        Sent write = sent.get();
-        sent = Optional.empty();
-        // After a failure, the lines that were read ahead do not count.
-        long leasedSoFar = leased;
-        leased = write.leased();
-        Result result = write.result().get();
+        chunks++;
+        unwritten = chunkStart;
+        Result result = series.run(chunks, command);
         if (result.hasRefused()) {
             throw WriteRefusals.of(result.getRefused());
         }
-        leased = leasedSoFar;
         unwritten = 0;
-        imported += write.entries();
+        imported += entries;
         revision = result.getRevision();
     }
 }
