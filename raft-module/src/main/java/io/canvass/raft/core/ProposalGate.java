@@ -5,9 +5,9 @@ package io.canvass.raft.core;
  * sync on each replica. Safety never depends on the advice. Owned by {@link Replication}.
  *
  * <p>A held proposal would have queued behind the earlier batch anyway, at a disk, a link or a processor. It therefore loses
- * little more than a round trip, and the gate closes only while round trips are a small part of a commit's time, and several
- * proposals arrive in that time. The gate times one batch at a time to find that out. It waits for the commit and not for this
- * leader's sync, so a slow minority holds nothing up, even if the leader belongs to it.
+ * little more than a round trip. The gate closes only while round trips are a small part of a commit's time, and
+ * several proposals arrive in that time. The gate times one batch at a time to find that out. It waits for the commit
+ * and not for this leader's sync, so a slow minority holds nothing up, even if the leader belongs to it.
  */
 final class ProposalGate {
     /** A batch of this size is not held. It gains little by growing, and its transfer should overlap the previous sync. */

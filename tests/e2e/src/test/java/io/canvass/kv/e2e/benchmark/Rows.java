@@ -18,8 +18,8 @@ final class Rows {
     private Rows() {}
 
     /**
-     * The other rows need the keys of the first. The cold rows precede the warm-ups, the memory is measured before the large
-     * requests, and the faults come last.
+     * The other rows need the keys of the first. The cold rows precede the warm-ups, the memory is measured before
+     * the large requests, and the faults come last.
      */
     static List<Row> all(Floor floor, String tool, int pairs) {
         double read = floor.millis(1, 0);
