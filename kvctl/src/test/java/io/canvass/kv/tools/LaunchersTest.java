@@ -24,11 +24,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LaunchersTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath();
 
-    @TempDir
     private Path home;
 
+    /** A CI server may put "=" into a folder's name. {@code env} takes such a path for a variable. */
     @BeforeEach
-    void install() throws IOException {
+    void install(@TempDir Path folder) throws IOException {
+        home = folder.resolve("os=linux");
         Path java = script("runtime/bin/java", "#!/bin/sh\necho \"$LC_ALL\" \"$@\"\n");
         Files.copy(Path.of(System.getProperty("java.home"), "release"), home.resolve("runtime/release"));
         script("app/canvass.jar", "");
