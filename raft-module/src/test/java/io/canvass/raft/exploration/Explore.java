@@ -77,7 +77,7 @@ public final class Explore {
         if (finding != null) {
             System.out.println();
             finding.walk().lines().forEach(System.out::println);
-            System.out.println("\nbin/explore " + bounds + (bounds.toString().isEmpty() ? "" : " ") + SHOW + " \""
+            System.out.println("\nscripts/explore " + bounds + (bounds.toString().isEmpty() ? "" : " ") + SHOW + " \""
                     + finding.walk().path() + "\" replays it");
         }
         return finding == null;
