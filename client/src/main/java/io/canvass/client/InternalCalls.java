@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
@@ -113,14 +114,17 @@ public final class InternalCalls implements AutoCloseable {
 
     private Response<Body> attempt(URI server, Message message, String token) throws InterruptedException {
         long sentNanos = System.nanoTime();
+        HttpRequest request = Calls.request(server, message.request, token).timeout(timeout).build();
         try {
-            HttpResponse<InputStream> response = connections.http()
-                    .send(Calls.request(server, message.request, token).timeout(timeout).build(), HttpResponse.BodyHandlers.ofInputStream());
+            HttpResponse<InputStream> response = connections.http().send(request, HttpResponse.BodyHandlers.ofInputStream());
             // There is no body if a proxy demands credentials for a tunnel.
             InputStream body = Objects.requireNonNullElse(response.body(), InputStream.nullInputStream());
             return new Response<>(response.statusCode(), response.headers(), new Body(body, sentNanos));
         } catch (IOException e) {
             throw failure(server, message, e);
+        } catch (IllegalArgumentException e) {
+            // The JDK reports a malformed Content-Length in this way, after the request was sent.
+            throw failure(server, message, new IOException(e.getMessage(), e));
         }
     }
 
@@ -160,7 +164,11 @@ public final class InternalCalls implements AutoCloseable {
             try {
                 return reading.from(in);
             } catch (IOException e) {
-                throw late.isDone() ? new HttpTimeoutException("the response took longer than " + timeout.toSeconds() + " s") : e;
+                if (late.isDone()) {
+                    throw new HttpTimeoutException("the response took longer than " + timeout.toSeconds() + " s");
+                }
+                // The JDK's own message is only "closed".
+                throw e.getCause() == null ? e : new IOException(e.getCause().getMessage(), e);
             } finally {
                 late.cancel(false);
             }

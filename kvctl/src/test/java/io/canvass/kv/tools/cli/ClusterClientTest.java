@@ -1,16 +1,21 @@
 package io.canvass.kv.tools.cli;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.KeyManager;
@@ -24,6 +29,8 @@ import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -78,6 +85,30 @@ class ClusterClientTest {
             Duration round = Duration.ofSeconds(1);
             assertThatThrownBy(() -> NodeUrls.choose(urls, credentials, Duration.ofHours(1), PROBE, round))
                     .hasMessageContainingAll("None of the 2 nodes answers", urls.getLast().toString(), "timed out");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc, For input string", "10, content-length: 10"})
+    void aMalformedOrCutResponseLeavesAChangeUnknownAndNamesItsFault(String length, String fault) throws Exception {
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var client = new ClusterClient(URI.create("http://localhost:" + node.getLocalPort()), LONG, credentials)) {
+            FutureTask<Long> served = new FutureTask<>(() -> {
+                try (Socket socket = node.accept()) {
+                    var request = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+                    long lines = request.lines().takeWhile(line -> !line.isEmpty()).count();
+                    socket.getOutputStream()
+                            .write(("HTTP/1.1 200 OK\r\nContent-Length: " + length + "\r\n\r\n{}").getBytes(StandardCharsets.UTF_8));
+                    return lines;
+                }
+            });
+            Thread.startVirtualThread(served);
+
+            assertThatThrownBy(() -> client.change("DELETE", "/", Map.of()))
+                    .hasMessageContainingAll(fault, "may have been applied")
+                    .isInstanceOfSatisfying(ToolException.class,
+                            failure -> assertThat(failure.exitStatus()).isEqualTo(ExitStatus.UNKNOWN));
+            assertThat(served.get()).isPositive();
         }
     }
 
