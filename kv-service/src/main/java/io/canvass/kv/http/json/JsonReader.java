@@ -223,7 +223,14 @@ public final class JsonReader implements AutoCloseable {
 
     /** Returns null at the end of the input. Throws if the input ends inside a value. */
     private JsonToken next() {
-        return guarded(json::nextToken);
+        return guarded(() -> {
+            try {
+                return json.nextToken();
+            } catch (StreamConstraintsException _) {
+                // A string is read later, so the limit for values is not the cause.
+                throw QueryParameters.invalid(what + " has a name or a number that is too long.");
+            }
+        });
     }
 
     private ProblemException notUtf8() {

@@ -12,6 +12,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +39,19 @@ class JsonTextTest {
         assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(() -> read("{\"value\":\"" + escaped + "\"}"))
                 .satisfies(e -> assertThat(e.problem().detail()).contains("unpaired surrogate"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"%s":""}      | 1000    | is not known here
+            {"%s":""}      | 100000  | a name or a number that is too long
+            {"value":%s}   | 100000  | a name or a number that is too long
+            {"value":"%s"} | 2000000 | exceeds the size limit for keys and values
+            """)
+    void onlyALongStringIsRefusedWithTheLimitForValues(String body, int digits, String refusal) {
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> read(body.formatted("1".repeat(digits))))
+                .withMessageContaining(refusal);
     }
 
     /** An import reads each line by itself. The decoder still takes 8 KiB. */
