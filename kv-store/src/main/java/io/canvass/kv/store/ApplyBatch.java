@@ -202,7 +202,7 @@ final class ApplyBatch implements AutoCloseable {
     }
 
     void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
-        change(KeyLayout.PUT, key);
+        change(KeyLayout.PUT, key, before);
         if (!before.exists()) {
             counted.add(new CountTable.Change(key, revision, 1));
         }
@@ -227,7 +227,7 @@ final class ApplyBatch implements AutoCloseable {
     }
 
     void delete(byte[] key, KeyState before) throws RocksDBException {
-        change(KeyLayout.DELETE, key);
+        change(KeyLayout.DELETE, key, before);
         deletions.add(new DeletedKeys.Deletion(key, before, revision));
         counted.add(new CountTable.Change(key, revision, -1));
         folderUsage.deleted(key);
@@ -293,7 +293,7 @@ final class ApplyBatch implements AutoCloseable {
 
     void lockChanged(LockName lock) {
         byte[] key = ByteBuffer.allocate(1 + lock.name().length).put(lock.space()).put(lock.name()).array();
-        change(KeyLayout.LOCK, key);
+        change(KeyLayout.LOCK, key, KeyState.ABSENT);
         feed.add(revision, KeyLayout.LOCK, key, new byte[0]);
     }
 
@@ -301,10 +301,11 @@ final class ApplyBatch implements AutoCloseable {
         return feed;
     }
 
-    private void change(byte kind, byte[] key) {
+    private void change(byte kind, byte[] key, KeyState before) {
         revision = revisionOfChange();
         changes.add(KeyLayout.change(kind, key));
-        queued.add(new ChangeQueue.Change(revision, new KeyLayout.Changed(kind, key), kind == KeyLayout.LOCK ? 0 : storedBytes(key)));
+        queued.add(new ChangeQueue.Change(
+                revision, new KeyLayout.Changed(kind, key), before.modRevision(), kind == KeyLayout.LOCK ? 0 : storedBytes(key)));
     }
 
     private int storedBytes(byte[] key) {

@@ -17,8 +17,11 @@ final class ChangeQueue {
 
     private static final long OFF = Long.MAX_VALUE;
 
-    /** @param replacedBytes the length of the record of {@code versions} that the change replaced, or {@link RecentKeys#UNKNOWN} */
-    record Change(long revision, KeyLayout.Changed changed, int replacedBytes) {
+    /**
+     * @param replacedRevision the revision of the value that the change replaced; 0 if it had none, or that is not known
+     * @param replacedBytes the length of the record of {@code versions} that the change replaced, or {@link RecentKeys#UNKNOWN}
+     */
+    record Change(long revision, KeyLayout.Changed changed, long replacedRevision, int replacedBytes) {
         int heapBytes() {
             return CHANGE_BYTES + changed.key().length;
         }

@@ -23,7 +23,7 @@ import org.rocksdb.ReadOptions;
  * snapshot, and for data of any release.
  *
  * <p>New changes come through the {@link ChangeQueue}, with the size of what they replaced if their key was cached. For
- * any other change, finding that version takes a seek. If a step has more than {@value #STEP_SEEKS} such changes, it
+ * any other change, that version must be read. If a step has more than {@value #STEP_SEEKS} such changes, it
  * looks up only a sample, and the result is an estimate. While such changes create keys, it asks the index first,
  * which is many times smaller than the versions and has filters.
  *
@@ -216,7 +216,7 @@ public final class HistorySize {
             for (; rows.isValid() && changes.size() < STEP_CHANGES && keyBytes < STEP_KEY_BYTES; rows.next()) {
                 long revision = KeyLayout.number(rows.key());
                 for (KeyLayout.Changed changed : KeyLayout.changed(rows.value())) {
-                    changes.add(new Change(revision, changed, RecentKeys.UNKNOWN));
+                    changes.add(new Change(revision, changed, 0, RecentKeys.UNKNOWN));
                     keyBytes += changed.key().length;
                 }
             }
@@ -258,6 +258,11 @@ public final class HistorySize {
         byte[] key = change.changed().key();
         if (kind != KeyLayout.PUT && kind != KeyLayout.DELETE) {
             return freedBy(change, 0);
+        }
+        if (change.replacedRevision() > 0) {
+            // A lookup skips most files by their filters. A seek reads a block of each.
+            byte[] row = KeyLayout.versionKey(key, change.replacedRevision());
+            return freedBy(change, Math.max(0, database.length(database.versions(), options, row, new byte[1])));
         }
         KeySpan before = KeyLayout.versionsUpTo(key, change.revision() - 1);
         try (Cursor older = database.cursor(database.versions(), options, before)) {

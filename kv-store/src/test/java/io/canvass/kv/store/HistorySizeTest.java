@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
@@ -84,11 +85,16 @@ class HistorySizeTest extends StoreTest {
         assertThat(measured(new HistorySize(store))).isEqualTo(before);
     }
 
-    @Test
-    void changesOfCachedKeysAreNotReadBack() throws RocksDBException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void newChangesOfExistingKeysTakeNoSeek(boolean cached) throws RocksDBException {
         store.close();
         store = KvStore.open(directory.resolve("unflushed"));
         write(50, i -> put("key/" + i, 0));
+        if (!cached) {
+            store.close();
+            store = KvStore.open(directory.resolve("unflushed"));
+        }
         HistorySize size = new HistorySize(store);
         size.measure();
         write(400, i -> i % 7 == 0 ? TestLog.delete("key/" + i % 50) : put("key/" + i % 50, i));
