@@ -33,7 +33,6 @@ import tools.jackson.core.JsonGenerator;
 /** Roles and principals as JSON. */
 final class AuthJson {
     static final int MAX_BODY_BYTES = 64 * 1024;
-    static final int MAX_TEXT_CHARACTERS = 16 * 1024;
 
     private AuthJson() {}
 
@@ -158,8 +157,7 @@ final class AuthJson {
     private static void read(HttpServletRequest request, Consumer<JsonReader> reading) throws IOException {
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
         try (InputStream body = RequestBody.bounded(request, MAX_BODY_BYTES);
-                JsonReader json = new JsonReader(
-                        "The body", new ByteArrayInputStream(body.readAllBytes()), MAX_TEXT_CHARACTERS)) {
+                JsonReader json = new JsonReader("The body", new ByteArrayInputStream(body.readAllBytes()))) {
             json.begin();
             reading.accept(json);
             json.end();

@@ -63,7 +63,7 @@ final class DeclarationRequests implements Endpoints {
         String name = header(request, Source.NAME_HEADER);
         String path = header(request, PATH_HEADER);
         Declaration declared;
-        try (JsonReader json = new JsonReader("The declaration", RequestBody.bounded(request, MAX_BODY_BYTES), AuthJson.MAX_TEXT_CHARACTERS)) {
+        try (JsonReader json = new JsonReader("The declaration", RequestBody.bounded(request, MAX_BODY_BYTES))) {
             declared = new DeclarationJson(json).read(query, name, path);
         }
         AuthState before = security.auth();

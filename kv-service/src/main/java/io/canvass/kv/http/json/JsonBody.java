@@ -52,7 +52,7 @@ public final class JsonBody {
             return;
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
-        try (JsonReader json = new JsonReader("The body", new ByteArrayInputStream(body), MAX_BYTES)) {
+        try (JsonReader json = new JsonReader("The body", new ByteArrayInputStream(body))) {
             json.begin();
             json.object(known, name -> member.accept(name, json));
             json.end();

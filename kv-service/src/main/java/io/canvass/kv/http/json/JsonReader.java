@@ -41,20 +41,33 @@ import tools.jackson.core.util.JsonRecyclerPools;
  */
 public final class JsonReader implements AutoCloseable {
     private static final int KEPT_BUFFERS = 8;
+    private static final int MAX_TEXT_CHARS = 16 * 1024;
     /** One factory for each of the few limits that callers use. */
     private static final Map<Integer, JsonFactory> FACTORIES = new ConcurrentHashMap<>();
 
     private final String what;
+    private final boolean hasValues;
     private final UnicodeReader input;
     private final JsonParser json;
     private final List<String> place = new ArrayList<>();
 
     /**
+     * Reads a text without stored values, whose strings have at most {@value #MAX_TEXT_CHARS} characters.
+     *
      * @param what names the input in error messages, such as "The body"
-     * @param maxTextChars the maximum string length; a longer string gets 413 {@code value-too-large}
      */
-    public JsonReader(String what, InputStream in, int maxTextChars) {
+    public JsonReader(String what, InputStream in) {
+        this(what, in, MAX_TEXT_CHARS, false);
+    }
+
+    /** @param maxValueChars the maximum string length; a longer string gets 413 {@code value-too-large} */
+    public JsonReader(String what, InputStream in, int maxValueChars) {
+        this(what, in, maxValueChars, true);
+    }
+
+    private JsonReader(String what, InputStream in, int maxTextChars, boolean hasValues) {
         this.what = what;
+        this.hasValues = hasValues;
         try {
             // Jackson's own decoder lets some malformed UTF-8 pass.
             this.input = TextFile.reader(in);
@@ -241,6 +254,9 @@ public final class JsonReader implements AutoCloseable {
         try {
             return step.get();
         } catch (StreamConstraintsException e) {
+            if (!hasValues) {
+                throw invalid("has more than " + MAX_TEXT_CHARS + " characters");
+            }
             throw Problem.of(ProblemType.VALUE_TOO_LARGE, subject() + " exceeds the size limit for keys and values. Nothing"
                     + " was done. Store less, or raise " + CommandLimits.VALUE_PROPERTY + " on every node.")
                     .withMembers(members -> members.writeStringProperty("property", CommandLimits.VALUE_PROPERTY))

@@ -54,6 +54,20 @@ class JsonTextTest {
                 .withMessageContaining(refusal);
     }
 
+    @Test
+    void aTextWithoutValuesNamesItsOwnLimit() {
+        byte[] body = "[\"%s\", \"%s\"]".formatted("a".repeat(16_384), "a".repeat(16_385)).getBytes(StandardCharsets.UTF_8);
+        List<String> texts = new ArrayList<>();
+        try (JsonReader json = new JsonReader("The body", new ByteArrayInputStream(body))) {
+            json.begin();
+
+            assertThatExceptionOfType(ProblemException.class)
+                    .isThrownBy(() -> json.array(() -> texts.add(json.text())))
+                    .withMessageContaining("has more than 16384 characters");
+        }
+        assertThat(texts).hasSize(1);
+    }
+
     /** An import reads each line by itself. The decoder still takes 8 KiB. */
     @Test
     void aSmallTextNeedsNoNewParserBuffers() {
