@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -27,6 +29,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 import org.springframework.util.Assert;
 
 import static io.canvass.spring.StoredFolder.awaitStale;
@@ -107,6 +110,40 @@ class ConfigCloudIT {
             folder.change(app, "shop.yml", "color: blue");
             assertThat(component.getInstances()).isEmpty();
             assertThat(app.getBean(App.class).seen).hasSize(4).doesNotContain("closed a pool");
+        }
+    }
+
+    static class ReadsAtStartup extends App {
+        ReadsAtStartup(Environment environment) {
+            seen.add(environment.getProperty(environment.getRequiredProperty("read"), ""));
+        }
+    }
+
+    /** Spring Boot's migrator looks up each deprecated name, and one of those is the parent of Gateway's routes. */
+    @ParameterizedTest
+    @CsvSource({
+        "spring, false",
+        "spring.cloud.discovery, false",
+        "spring.cloud.discovery.client.simple, false",
+        "spring.cloud.discovery.client.simple.instances, true",
+        "spring.cloud.discovery.client.simple.instances.new, true",
+        "spring.cloud.discovery.client.simple.instances.new[0].host, true",
+        "spring.cloud.discovery.client.simple.instances.other, false"
+    })
+    void aRefreshedValueNeedsARestartOnlyIfTheStartReadItsOwnPart(String read, boolean restart) {
+        folder.put("shop.yml", "color: green");
+        try (var app = folder.start(ReadsAtStartup.class, "read=" + read)) {
+            folder.change(app, "shop.yml", INSTANCE + "new: [{host: b}]");
+            assertThat(StoredFolder.health(app).contains(INSTANCE + "new[0].host")).isEqualTo(restart);
+        }
+    }
+
+    @Test
+    void aValueThatIsNotRefreshedNeedsARestartIfTheStartReadItsParent() {
+        folder.put("shop.yml", "color: green");
+        try (var app = folder.start(ReadsAtStartup.class, "read=spring")) {
+            folder.change(app, "shop.yml", INSTANCE + "new: [{host: b}]\nspring.color: blue");
+            assertThat(StoredFolder.health(app)).contains("restart=[spring.color]");
         }
     }
 

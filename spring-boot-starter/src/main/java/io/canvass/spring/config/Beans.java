@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -263,8 +264,11 @@ final class Beans {
         Set<String> once = Name.lettersOf(imports.reads().atStartup());
         once.addAll(Name.lettersOf(injectedNames(factory::containsSingleton)));
         // A name below one that was read counts too, because a binder looks up only the names below a prefix that
-        // exist.
-        return changed.stream().filter(inFixedBean.or(name -> !name.isStarters() && name.isUnder(once))
+        // exist. The parents of a followed prefix do not count for it: Spring Boot's migrator looks up one of them.
+        Set<String> onceInFollowed =
+                once.stream().filter(read -> followed.stream().anyMatch(read::startsWith)).collect(Collectors.toSet());
+        Predicate<Name> wasRead = name -> name.isUnder(name.isUnder(followed) ? onceInFollowed : once);
+        return changed.stream().filter(inFixedBean.or(name -> !name.isStarters() && wasRead.test(name))
                 .or(name -> imports.activation().wasNeededEarly(name.text()))).map(Name::text).toList();
     }
 
