@@ -99,6 +99,15 @@ class PortabilityTest {
         scripts.forEach((name, text) -> assertThat(text.lines().filter(GNU_ONLY.asPredicate())).as(name).isEmpty());
     }
 
+    /** ShellCheck follows the comment, so it does not notice a wrong path in the command. */
+    @Test
+    void eachScriptReadsTheFileThatShellCheckFollows() throws IOException {
+        Pattern source = Pattern.compile("# shellcheck source=(\\S+)\n *\\. \"?(?:\\$\\w+/)?([^\"\\s]+)");
+        assertThat(files(".ci", "bin", "scripts").values().stream().flatMap(text -> source.matcher(text).results()))
+                .isNotEmpty()
+                .allSatisfy(found -> assertThat(found.group(1)).endsWith(found.group(2)));
+    }
+
     /** The text of each file below these paths, by its name. */
     private static Map<String, String> files(String... paths) throws IOException {
         Map<String, String> texts = new TreeMap<>();
