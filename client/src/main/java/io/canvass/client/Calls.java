@@ -186,10 +186,6 @@ final class Calls implements AutoCloseable {
         return builder.method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
     }
 
-    HttpClient http() {
-        return connections.http();
-    }
-
     Connections connections() {
         return connections;
     }

@@ -1,5 +1,7 @@
 package io.canvass.client;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -78,6 +80,16 @@ final class Connections {
             pool = new Pool();
         }
         return http;
+    }
+
+    /** Returns when the headers have arrived. */
+    HttpResponse<InputStream> stream(HttpRequest request) throws IOException, InterruptedException {
+        try {
+            return http().send(request, HttpResponse.BodyHandlers.ofInputStream());
+        } catch (IllegalArgumentException e) {
+            // The JDK reports a malformed Content-Length in this way, after the request was sent.
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** The response is complete as soon as the subscriber has a body, which may be a stream. */

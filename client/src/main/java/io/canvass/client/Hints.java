@@ -46,6 +46,10 @@ final class Hints {
         if (failure instanceof HttpConnectTimeoutException) {
             return "the connection timed out";
         }
+        // The JDK's stream of a body says only "closed".
+        if (failure != null && "closed".equals(failure.getMessage()) && failure.getCause() != null) {
+            return reason(failure.getCause());
+        }
         // The JDK quotes the bytes that it received, which may be binary.
         return failure instanceof ProtocolException
                 ? "the response is not HTTP/1.1, so it is not from Canvass's HTTP API. Use the node's HTTP port, not its peer port"

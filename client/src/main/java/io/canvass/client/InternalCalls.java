@@ -116,15 +116,12 @@ public final class InternalCalls implements AutoCloseable {
         long sentNanos = System.nanoTime();
         HttpRequest request = Calls.request(server, message.request, token).timeout(timeout).build();
         try {
-            HttpResponse<InputStream> response = connections.http().send(request, HttpResponse.BodyHandlers.ofInputStream());
+            HttpResponse<InputStream> response = connections.stream(request);
             // There is no body if a proxy demands credentials for a tunnel.
             InputStream body = Objects.requireNonNullElse(response.body(), InputStream.nullInputStream());
             return new Response<>(response.statusCode(), response.headers(), new Body(body, sentNanos));
         } catch (IOException e) {
             throw failure(server, message, e);
-        } catch (IllegalArgumentException e) {
-            // The JDK reports a malformed Content-Length in this way, after the request was sent.
-            throw failure(server, message, new IOException(e.getMessage(), e));
         }
     }
 

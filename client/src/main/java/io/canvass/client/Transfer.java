@@ -218,7 +218,7 @@ final class Transfer<T> implements Open {
         HttpRequest template = calls.to(node, request, calls.timeout());
         HttpRequest.Builder builder = HttpRequest.newBuilder(template.uri()).method(request.method(), content);
         template.headers().map().forEach((name, values) -> values.forEach(value -> builder.header(name, value)));
-        HttpResponse<InputStream> response = calls.http().send(builder.build(), HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> response = calls.connections().stream(builder.build());
         // There is no body if a proxy demands credentials for a tunnel.
         body = Objects.requireNonNullElse(response.body(), InputStream.nullInputStream());
         if (response.statusCode() != 200 || !Reply.mayBeFromCanvass(response.statusCode(), response.headers())) {

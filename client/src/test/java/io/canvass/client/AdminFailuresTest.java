@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,6 +51,22 @@ class AdminFailuresTest {
                 CanvassClient client = CanvassClient.of(one.url(), other.url())) {
             assertThat(client.admin().exportKeys("", folder.resolve("export"))).isOne();
             assertThat(folder.resolve("export")).content().startsWith(EXPORT).endsWith("1}\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc, For input string", "10, content-length: 10"})
+    void aMalformedOrCutDownloadGoesToEachNodeAndNamesItsFault(String length, String fault, @TempDir Path folder) {
+        RawServer.Script script =
+                RawServer.sends("HTTP/1.1 200 OK|" + Reply.REQUEST_ID + ": 1|Content-Length: " + length + "||{}$");
+        try (RawServer one = new RawServer(script);
+                RawServer other = new RawServer(script);
+                CanvassClient client = CanvassClient.of(one.url(), other.url())) {
+            CanvassException failure =
+                    catchThrowableOfType(CanvassException.class, () -> client.admin().backup(folder.resolve("backup")));
+            assertThat(failure).isInstanceOf(UnavailableException.class).hasMessageContaining(fault);
+            assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
+            assertThat(List.of(one.count("GET"), other.count("GET"))).containsOnly(1L);
         }
     }
 

@@ -360,9 +360,9 @@ class FeedbackTest {
     void theJdksLimitOnConnectingFollowsThePatience() {
         Calls calls = client(Nodes.PATIENCE);
         calls.nodes().patience().took(Duration.ofSeconds(6).toNanos());
-        assertThat(calls.http().connectTimeout()).contains(Duration.ofSeconds(12));
+        assertThat(calls.connections().http().connectTimeout()).contains(Duration.ofSeconds(12));
 
         clock.addAndGet(Patience.LIMIT.toNanos());
-        assertThat(calls.http().connectTimeout()).contains(Nodes.CONNECT_TIMEOUT);
+        assertThat(calls.connections().http().connectTimeout()).contains(Nodes.CONNECT_TIMEOUT);
     }
 }
