@@ -14,10 +14,10 @@ restore_dates() {
 
 # node_java FLAG...: a JVM with a node's flags, but none from the environment. as_user is a command that changes the user.
 as_user=""
-node_java() {
-    $as_user env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS -u NOTIFY_SOCKET "$canvass_home/runtime/bin/java" \
-        "@$canvass_home/app/jvm.options" -cp "$canvass_home/app/canvass.jar" "$@"
-}
+node_java() (
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS NOTIFY_SOCKET
+    $as_user "$canvass_home/runtime/bin/java" "@$canvass_home/app/jvm.options" -cp "$canvass_home/app/canvass.jar" "$@"
+)
 
 # fits CACHE [FLAG]...
 fits() (

@@ -33,8 +33,10 @@ class LaunchersTest {
         Path java = script("runtime/bin/java", "#!/bin/sh\necho \"$LC_ALL\" \"$@\"\n");
         Files.copy(Path.of(System.getProperty("java.home"), "release"), home.resolve("runtime/release"));
         script("app/canvass.jar", "");
-        script("bin/kvctl", Files.readString(ROOT.resolve("distribution/bin/kvctl")));
-        script("share/cache.sh", Files.readString(ROOT.resolve("distribution/share/cache.sh")));
+        for (String name :
+                List.of("bin/kvctl", "bin/canvass", "share/cache.sh", "share/service.sh", "share/install.sh")) {
+            script(name, Files.readString(ROOT.resolve("distribution/" + name)));
+        }
         script("image", Files.readString(ROOT.resolve("docker/kvctl")).replace("/app/bin/tool-java", java.toString()));
     }
 
@@ -59,6 +61,17 @@ class LaunchersTest {
     @Test
     void theJvmGetsAUtf8LocaleAndLearnsTheCallers() {
         assertThat(launch("status")).allSatisfy(out -> assertThat(out).startsWith("C.UTF-8 ").contains(" -Dcanvass.caller.lc-all=POSIX "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"run, -XX:AOTCache=", "check, kvctl check-settings"})
+    void aNodeStartsWithItsCacheAndWithoutTheEnvironmentsFlags(String command, String argument) throws IOException {
+        script("runtime/bin/java", "#!/bin/sh\necho \"[${JAVA_TOOL_OPTIONS:-}]\" \"$@\"\n");
+        script("app/canvass.aot", "a cache");
+        List<String> words = List.of("env", "JAVA_TOOL_OPTIONS=-Xmx1g", "bin/canvass", command);
+        assertThat(Shell.run(home, Duration.ofMinutes(1), words).out())
+                .startsWith("[] ")
+                .contains(argument, " -Xmx1g ");
     }
 
     private List<String> launch(String command) {

@@ -118,7 +118,7 @@ public final class Repository {
     /** @param launcher the words before the command */
     private static List<String> prepare(Path jar, List<String> launcher) {
         List<String> command = new ArrayList<>(launcher);
-        command.addAll(List.of(root().resolve("bin/lib/prepare-app").toString(), java(), jar.toString()));
+        command.addAll(List.of("bin/lib/prepare-app", java(), jar.toString()));
         command.addAll(jvmFlags());
         Shell.Result prepared = Shell.run(root(), Duration.ofMinutes(5), command);
         assertThat(prepared.exitValue()).as("%s", prepared).isZero();
