@@ -144,6 +144,17 @@ class TokensTest {
     }
 
     @Test
+    void aLongStringInARoleOrADeclarationNamesItsOwnLimit() {
+        String rights = "\"rights\":[{\"right\":\"read\",\"prefix\":\"" + "x".repeat(16_385) + "\"}]";
+        for (Wire.Reply reply : List.of(
+                admin("PUT", "/v1/auth/roles/r", "{" + rights + "}"),
+                admin("POST", "/v1/auth/apply", "{\"roles\":[{\"name\":\"r\"," + rights + "}]}"))) {
+            assertThat(reply.status()).isEqualTo(400);
+            assertThat(reply.text()).contains("has more than 16384 characters");
+        }
+    }
+
+    @Test
     void theAuditLogRecordsChangesAndDenials() {
         String reader = new Rights(server.store()).token("reader", Rights.grant(Right.READ, "a"));
         long before = admin("GET", "/v1/audit", "").json().path("newest").asLong();
