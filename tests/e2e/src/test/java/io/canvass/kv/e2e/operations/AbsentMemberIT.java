@@ -28,7 +28,7 @@ class AbsentMemberIT {
     @Test
     void neitherAnAbsentNorAnOlderMemberLowersWhatTheClusterCanDo() {
         LocalNode leader = cluster.awaitLeader();
-        assertNewestProtocol(leader);
+        await().atMost(LIMIT).untilAsserted(() -> assertNewestProtocol(leader));
         LocalNode older = cluster.add("kv-2", "--kv.raft.protocol-version=" + Commands.FLOOR);
         String member = "{\"id\":\"kv-2\",\"address\":\"" + older.settings().peerAddress()
                 + "\",\"promote\":\"manual\"}";
@@ -50,10 +50,12 @@ class AbsentMemberIT {
                 .isZero();
     }
 
+    /** Below protocol 16, a declaration marks its entries with its former path, and not with its name. */
     private static void assertNewestProtocol(LocalNode leader) {
-        await("the newest protocol for each member").atMost(LIMIT).untilAsserted(() -> assertThat(
-                        leader.http().get(leader.url() + "/v1/cluster").json().required("members"))
-                .extracting(member -> member.at("/peerProtocol/max").asInt(0))
-                .containsOnly(Commands.NEWEST_VERSION));
+        Http.Reply reply = leader.http().send("POST", leader.url() + "/v1/auth/apply", """
+                {"name": "team", "formerly": ["old/path"], "roles": [{"name": "app", "rights": [{"right": "monitor"}]}]}
+                """);
+        assertThat(reply.isSuccess()).as(reply.body()).isTrue();
+        assertThat(leader.http().get(leader.url() + "/v1/auth/roles/app").body()).contains("[\"team\"]");
     }
 }
