@@ -133,6 +133,8 @@ class OutOfServiceIT {
 
         ManagedChannel client = connect(node);
         await().atMost(LIMIT).until(() -> leader.http().delete(leader.url() + "/v1/cluster/members/" + node.id()).isSuccess());
+        // The node sheds its clients when it gets the entry, but counts as removed only when it learns of the commit.
+        ProbeAnswers.await(node, ProbeAnswers.NOT_READY, "removed");
         assertOutOfService(node, "removed", client);
     }
 
