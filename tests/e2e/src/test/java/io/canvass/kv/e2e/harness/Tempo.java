@@ -7,7 +7,7 @@ import java.util.List;
 public enum Tempo {
     /** The default timeouts. The test needs the machine for itself. */
     PRODUCTION(1, 200),
-    /** For a machine that runs other tests too. All times are longer by one factor, so they keep their order. */
+    /** For a machine that runs other tests too. All settings are longer by one factor, so they keep their order. */
     PATIENT(4, 30);
 
     private final int factor;
