@@ -16,6 +16,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class DetourFaults {
     private static final int VALUE_BYTES = 500_000;
     private static final int SNAPSHOT_BYTES = 200_000_000;
+    /** A slow machine cannot fill the default log in the seconds before a detour begins. */
+    private static final List<String> SMALL_LOG =
+            List.of("--kv.raft.log.compact-size=4MB", "--kv.raft.log.keep-size=1MB");
 
     private final ZonedCluster cluster;
     private final SplittableRandom random = new SplittableRandom(1);
@@ -26,7 +29,7 @@ final class DetourFaults {
 
     /** @param args the {@link Tempo}, and a node's JVM arguments */
     public static void main(String[] args) {
-        ZonedCluster.runAndExit(Tempo.valueOf(args[0]), List.of(args).subList(1, args.length), List.of(), cluster -> {
+        ZonedCluster.runAndExit(Tempo.valueOf(args[0]), List.of(args).subList(1, args.length), SMALL_LOG, cluster -> {
             DetourFaults faults = new DetourFaults(cluster);
             faults.writeMuchWhileALinkBreaks();
             faults.flapAndKillTheRelay();
@@ -47,14 +50,14 @@ final class DetourFaults {
         }
     }
 
-    /** By default, a compaction comes 64 MB of entries after the previous one, and drops the first half. */
+    /** The last write starts a compaction, which would drop entries that the victim lacks. */
     private boolean writeBeforeTheDetour() {
         NamespacedNode leader = cluster.awaitWhole();
         Victim victim = new Victim(cluster, cluster.after(leader));
-        store(leader, 22_000_000);
+        store(leader, 1_500_000);
         victim.breakLinkTo(leader);
         long last = leader.logIndex("lastIndex");
-        store(leader, 32_000_000);
+        store(leader, 2_000_000);
         boolean beforeTheDetour = !victim.takesADetour();
         until("a compaction", () -> leader.logIndex("firstIndex") > last + 1);
         // A snapshot would come before these entries.
