@@ -62,9 +62,10 @@ class AgedClusterIT {
         LocalNode first = CLUSTER.nodes().getFirst();
         CLUSTER.nodes().forEach(node -> fillers.add(Mounts.fill(node.settings().dataDir(), ROOM_BYTES)));
         AtomicInteger keys = new AtomicInteger();
-        // A refusal can be brief, while RocksDB rewrites its files.
+        // A disk can be low for a moment, while RocksDB rewrites its files. The leader then refuses writes until it
+        // has asked its peers again, which takes up to ten seconds.
         await("lasting refusals").atMost(SOON.multipliedBy(3)).pollInterval(Duration.ofMillis(10))
-                .during(Duration.ofSeconds(3)).until(() -> CLUSTER.nodes().stream().allMatch(node -> {
+                .during(Duration.ofSeconds(12)).until(() -> CLUSTER.nodes().stream().allMatch(node -> {
                     int key = keys.incrementAndGet();
                     boolean kept = key % 10 == 0;
                     return isRefused(writes.put(node, (kept ? "kept/" : "bulk/") + key, kept ? 100 : VALUE_BYTES));
