@@ -18,7 +18,7 @@ final class DetourFaults {
     private static final int SNAPSHOT_BYTES = 200_000_000;
     /** A slow machine cannot fill the default log in the seconds before a detour begins. */
     private static final List<String> SMALL_LOG =
-            List.of("--kv.raft.log.compact-size=4MB", "--kv.raft.log.keep-size=1MB");
+            List.of("--kv.raft.log.compact-size=4MB", "--kv.raft.log.keep-size=500KB");
 
     private final ZonedCluster cluster;
     private final SplittableRandom random = new SplittableRandom(1);
