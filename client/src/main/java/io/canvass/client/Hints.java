@@ -46,7 +46,7 @@ final class Hints {
         if (failure instanceof HttpConnectTimeoutException) {
             return "the connection timed out";
         }
-        // The JDK's stream of a body says only "closed".
+        // The JDK's body stream reports only "closed". Its cause has the reason.
         if (failure != null && "closed".equals(failure.getMessage()) && failure.getCause() != null) {
             return reason(failure.getCause());
         }

@@ -62,8 +62,8 @@ class AgedClusterIT {
         LocalNode first = CLUSTER.nodes().getFirst();
         CLUSTER.nodes().forEach(node -> fillers.add(Mounts.fill(node.settings().dataDir(), ROOM_BYTES)));
         AtomicInteger keys = new AtomicInteger();
-        // A disk can be low for a moment, while RocksDB rewrites its files. The leader then refuses writes until it
-        // has asked its peers again, which takes up to ten seconds.
+        // Free space can be low for a moment, while RocksDB rewrites its files. The leader then refuses writes until
+        // it has asked its peers again, which takes up to ten seconds.
         await("lasting refusals").atMost(SOON.multipliedBy(3)).pollInterval(Duration.ofMillis(10))
                 .during(Duration.ofSeconds(12)).until(() -> CLUSTER.nodes().stream().allMatch(node -> {
                     int key = keys.incrementAndGet();

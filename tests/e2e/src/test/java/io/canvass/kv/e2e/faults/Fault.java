@@ -167,8 +167,8 @@ final class Fault {
     }
 
     /**
-     * One and a half default election timeouts. At every tempo, a connection ends if its round trip exceeds 3 s. So
-     * the patient tempo gets only a little more than half of its election timeout.
+     * A connection ends if its round trip exceeds 3 s, at every tempo. So only {@link TimedFaultTable} exceeds the
+     * election timeout. The patient tempo exceeds half of it, which is enough for the slow leader's quick handover.
      */
     private static Duration congestedRoundTrip(Victim victim) {
         return Duration.ofMillis(victim.cluster().tempo() == Tempo.PRODUCTION ? 1500 : 2200);
