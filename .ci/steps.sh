@@ -7,7 +7,7 @@
 # Tests that need what this script cannot install: a container engine, or the right to mount or to create namespaces.
 MAY_SKIP='DockerIT|FullDiskIT|AgedClusterIT|TimedAgedCluster|ReadOnlyDiskIT|PowerCutIT|NetworkFaultsIT|FaultTableIT'
 MAY_SKIP+='|DetourFaultsIT|PreferredLeaderIT|TimedFaultTable|TimedStability|ReplacementIT|TimedReplacement'
-readonly MAY_SKIP+='|LargeStoreTasks|FleetIT'
+readonly MAY_SKIP+='|LargeStoreTasks|FleetIT|CongestedLeader'
 readonly TIER_BEGUN=target/tier-begun STEP_LOG=target/ci-step.log
 MAVEN=(mvn -B -ntp) RAM_DISK="" STRICT="" RESULTS="" PASSED="" FAILED="" PROVIDED=" "
 

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.canvass.kv.e2e.harness.Api;
 import io.canvass.kv.e2e.harness.NamespacedNode;
-import io.canvass.kv.e2e.harness.Tempo;
 
 import static io.canvass.kv.e2e.harness.Namespaces.shell;
 import static io.canvass.kv.e2e.harness.ZonedCluster.until;
@@ -154,24 +153,17 @@ final class Fault {
                         victim -> victim.roundTripMillis() > 75),
                 new Fault("slow-cpu", Kind.SLOWNESS, throttle, Victim::isPaused),
                 new Fault("congested-links", Kind.NETWORK, Fault::congest,
-                        victim -> victim.roundTripMillis() > congestedRoundTrip(victim).toMillis() * 2 / 3.0),
+                        victim -> victim.roundTripMillis() > victim.cluster().tempo().seconds(1).toMillis()),
                 new Fault("log-pipe-full", Kind.OUTPUT, Victim::fillLogPipe, Victim::waitsForLogPipe));
     }
 
-    /** The round trip grows in steps that are too small to be a silence. */
+    /** The round trip grows to one and a half election timeouts, in steps that are too small to be a silence. */
     private static void congest(Victim victim) {
+        Duration timeout = victim.cluster().tempo().seconds(1);
         for (int step = 1; step <= 30; step++) {
-            victim.cluster().links().delay(victim.node(), congestedRoundTrip(victim).multipliedBy(step).dividedBy(60));
-            Uninterruptibles.sleepUninterruptibly(victim.cluster().tempo().seconds(1).dividedBy(10));
+            victim.cluster().links().delay(victim.node(), timeout.multipliedBy(step).dividedBy(40));
+            Uninterruptibles.sleepUninterruptibly(timeout.dividedBy(10));
         }
-    }
-
-    /**
-     * A connection ends if its round trip exceeds 3 s, at every tempo. So only {@link TimedFaultTable} exceeds the
-     * election timeout. The patient tempo exceeds half of it, which is enough for the slow leader's quick handover.
-     */
-    private static Duration congestedRoundTrip(Victim victim) {
-        return Duration.ofMillis(victim.cluster().tempo() == Tempo.PRODUCTION ? 1500 : 2200);
     }
 
     private static List<Fault> ofMembership() {

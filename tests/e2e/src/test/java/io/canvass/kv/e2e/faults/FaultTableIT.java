@@ -26,13 +26,6 @@ class FaultTableIT {
     @Test
     @Tag("full")
     @DisabledIfSystemProperty(named = "canvass.rows", matches = ".+")
-    void neitherDoesALeaderWithCongestedLinks() throws IOException, InterruptedException {
-        run("leader:congested-links");
-    }
-
-    @Test
-    @Tag("full")
-    @DisabledIfSystemProperty(named = "canvass.rows", matches = ".+")
     void neitherDoesALostHostAHangingDiskAFailingConnectionOrARemoval() throws IOException, InterruptedException {
         run("leader:host-lost,leader:state-hangs,leader:peer-port-unreachable,follower:removed,"
                 + "leader:cannot-receive-large,follower:half-open-dialled");
